@@ -63,6 +63,15 @@ public final class Acls {
                                 covers(deny.pattern(), permission.pattern()) ? permission.pattern() : deny.pattern())));
     }
 
+    /** Whether the DENY rejects a part of what one of these ALLOWs grants. */
+    public boolean hasAllowBlockedBy(AclBinding deny) {
+        AclOperation denied = deny.entry().operation();
+        return on(deny.pattern())
+                .anyMatch(acl -> isAllow(acl)
+                        && shareClients(acl, deny)
+                        && (denied == AclOperation.ALL || includes(acl, denied)));
+    }
+
     /** Whether one ACL of the type applies to all of the permission. */
     public boolean has(AclPermissionType type, AclBinding permission) {
         return on(permission.pattern())

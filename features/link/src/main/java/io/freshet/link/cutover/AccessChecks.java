@@ -31,6 +31,9 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** The findings of the gate {@code access}: who may use the source, but would be locked out of this cluster. It blocks. */
 record AccessChecks(LinkContext context, Link link, SourceReader source) {
+    static final String CORRECT_OR_ACCEPT =
+            " This cluster may still grant what the source has revoked. Correct that, or compare the ACLs and add --accept access.";
+
     private static final String USER = "User:";
 
     List<String> findings(List<String> topics) {
@@ -96,12 +99,10 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
     }
 
     /** Why revocations at the source may be missing here. */
-    static List<String> unfollowed(FollowStatus status) {
+    static List<String> unfollowed(FollowStatus status, String advice) {
         return status.problems().stream()
                 .filter(problem -> problem.subject() == Subject.ACL || problem.subject() == Subject.SOURCE)
-                .map(
-                        problem -> MessageSummaries.of(problem.message())
-                                + " This cluster may still grant what the source has revoked. Correct that, or compare the ACLs and add --accept access.")
+                .map(problem -> MessageSummaries.of(problem.message()) + advice)
                 .toList();
     }
 

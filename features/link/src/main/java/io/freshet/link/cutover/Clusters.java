@@ -43,6 +43,9 @@ interface Clusters {
     /** From now on, records that reach the finished topics at the source are a problem. Completes with warnings, in whole sentences. */
     CompletableFuture<List<String>> watchSource(Link link);
 
+    /** Applies the source's latest revocations. Completes with what has prevented that, in whole sentences. */
+    CompletableFuture<List<String>> followAcls(Link link);
+
     /** What was revoked only in this cluster, in whole sentences. */
     CompletableFuture<List<String>> revocations(Link link, List<String> topics);
 

@@ -31,6 +31,9 @@ final class Commands {
             "Until the link's last topic is finished, an ACL that you remove at the source is still revoked here"
                     + " if it is for groups, or also covers an unfinished topic. Keep those of the applications that have moved.";
 
+    static final String COMPARE_ACLS =
+            " This cluster may still grant what the source has revoked; review the ACLs with kafka-acls.sh --list.";
+
     private final PhaseChanges changes;
     private final Clusters clusters;
     private final Gates gates;
@@ -246,12 +249,23 @@ final class Commands {
         return CopiedAcls.areLimited(selected.links(), selected.link().name());
     }
 
+    /** With --accept way-back, or after --source-is-lost, the source may be gone. */
+    static boolean needsSource(List<LinkedTopic> topics, CutoverRequest request) {
+        return !request.accepted().contains(Gate.WAY_BACK)
+                && topics.stream().anyMatch(topic -> topic.phase() == Phase.SWITCHED && topic.hasWayBack());
+    }
+
     /** @param isLast whether this ends the migration */
     private CutoverResult finishTopics(Selected selected, CutoverRequest request, boolean isLast) {
         List<LinkedTopic> topics = selected.in(Phase.SWITCHED);
         List<LinkedTopic> fed = topics.stream().filter(LinkedTopic::hasWayBack).toList();
         List<GateResult> results = new ArrayList<>(
                 fed.isEmpty() ? List.of() : gates.evaluate(GatedStep.FINISH, selected.link(), fed, request));
+        boolean needsSource = needsSource(topics, request);
+        // If the source is needed, the gate access does this, and fails without it.
+        List<String> unfollowed = needsSource || !selected.link().selection().acls()
+                ? List.of()
+                : warnings("reading the source's ACLs", clusters.followAcls(selected.link()), COMPARE_ACLS);
         if ((isLast && hasLimitedAcls(selected)) || selected.link().selection().acls()) {
             GatedStep step = isLast ? GatedStep.RELEASE_ACLS : GatedStep.KEEP_ACLS;
             results.addAll(gates.evaluate(step, selected.link(), topics, request));
@@ -260,9 +274,7 @@ final class Commands {
         if (!failed.isEmpty()) {
             return result(false, "Nothing was finished. " + failed, topics, results);
         }
-        String behind = fed.isEmpty() || request.accepted().contains(Gate.WAY_BACK)
-                ? ""
-                : new FeedWaits(clusters, clock).awaitFeed(selected.link(), fed);
+        String behind = needsSource ? new FeedWaits(clusters, clock).awaitFeed(selected.link(), fed) : "";
         if (!behind.isEmpty()) {
             String advice = " To finish although the source lacks records, add --accept way-back.";
             return result(false, "Nothing was finished. " + behind + advice, topics);
@@ -274,11 +286,11 @@ final class Commands {
                 .allMatch(now -> now != null && now.phase() == Phase.FINISHED)) {
             return result(false, "Nothing was finished. " + Handover.CONFLICT + "; retry.", topics);
         }
-        // With --accept way-back, the source may be gone. The follower then begins to watch it in its next round.
-        boolean hasSource = !fed.isEmpty() && !request.accepted().contains(Gate.WAY_BACK);
+        // Without the source, the follower begins to watch it in its next round.
         return result(true, "The topics are finished. The source no longer receives their records.", topics, results)
+                .warnIfSucceeded(unfollowed)
                 .warnIfSucceeded(
-                        hasSource
+                        needsSource
                                 ? warnings(
                                         "reading the source's end offsets",
                                         clusters.watchSource(selected.link()),

@@ -9,7 +9,6 @@ import io.freshet.link.follow.FollowStatuses;
 import io.freshet.link.schemas.SchemaFollower;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
-import io.freshet.link.state.Phase;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -69,7 +68,8 @@ final class LiveChecks implements Gates.Checks {
                                 : new SourceFence(context, link, source).findings(names, request.fences()));
             case ACCESS ->
                 step == GatedStep.RELEASE_ACLS || step == GatedStep.KEEP_ACLS
-                        ? clusters.beforeFinish(link, step == GatedStep.RELEASE_ACLS, hasSource(topics, request))
+                        ? clusters.beforeFinish(
+                                link, step == GatedStep.RELEASE_ACLS, Commands.needsSource(topics, request))
                         : clusters.read(link, source -> new AccessChecks(context, link, source).findings(names));
             case HISTORY -> history(step, link, topics);
             case CONTENT ->
@@ -83,12 +83,6 @@ final class LiveChecks implements Gates.Checks {
                         : clusters.reports(link, names)
                                 .thenCompose(reports -> clusters.read(link, source -> wayBack(source, reports, names)));
         };
-    }
-
-    /** With --accept way-back, the source may be gone. */
-    private static boolean hasSource(List<LinkedTopic> topics, CutoverRequest request) {
-        return !request.accepted().contains(Gate.WAY_BACK)
-                && topics.stream().anyMatch(topic -> topic.phase() == Phase.SWITCHED && topic.hasWayBack());
     }
 
     private CompletableFuture<List<String>> history(GatedStep step, Link link, List<LinkedTopic> topics) {

@@ -184,13 +184,21 @@ final class LiveClusters implements Clusters {
         return groups.narrowedAcls(link).remain();
     }
 
+    @Override
+    public CompletableFuture<List<String>> followAcls(Link link) {
+        return new FollowStatuses(context)
+                .refresh(link.name())
+                .thenApply(status -> AccessChecks.unfollowed(status, Commands.COMPARE_ACLS));
+    }
+
     /** With a source, a new round first applies its latest revocations. */
     CompletableFuture<List<String>> beforeFinish(Link link, boolean isLast, boolean hasSource) {
         boolean follows = hasSource && link.selection().acls();
         FollowStatuses statuses = new FollowStatuses(context);
         return (follows ? statuses.refresh(link.name()) : statuses.query(link.name()))
                 .thenCompose(status -> call(() -> {
-                    List<String> found = new ArrayList<>(follows ? AccessChecks.unfollowed(status) : List.of());
+                    List<String> found = new ArrayList<>(
+                            follows ? AccessChecks.unfollowed(status, AccessChecks.CORRECT_OR_ACCEPT) : List.of());
                     found.addAll(status.unappliedRevocations());
                     found.addAll(isLast ? AccessChecks.beforeRelease(context, link, groups) : List.of());
                     return found;

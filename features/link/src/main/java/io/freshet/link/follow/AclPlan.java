@@ -39,6 +39,8 @@ final class AclPlan {
     private final AclLedger before;
     private final Set<AclBinding> own;
     private final Set<AclBinding> seen;
+    private final Acls forms;
+    private final Set<AclBinding> needed;
 
     /** The fingerprints of what other links have scoped. An ACL that several links copy stays until the last one removes it. */
     private final Set<String> others;
@@ -87,6 +89,36 @@ final class AclPlan {
                 Stream.of(wanted, present, atSource).flatMap(Set::stream).collect(Collectors.toSet());
         own = AclLedger.among(known, before.created());
         seen = AclLedger.among(known, before.seen());
+        forms = new Acls(wanted);
+        needed = findNeededDenials();
+    }
+
+    private Set<AclBinding> findNeededDenials() {
+        List<AclBinding> lifted = only(
+                own,
+                acl -> !Acls.isAllow(acl)
+                        && present.contains(acl)
+                        && !wanted.contains(acl)
+                        && Acls.prefixOf(acl.pattern()) == null
+                        && !scope.narrow(acl).isEmpty()
+                        && !isReplaced(acl));
+        if (lifted.isEmpty()) {
+            return Set.of();
+        }
+        Set<AclBinding> withheld = stillWithheld();
+        Acls onlyHere = new Acls(only(
+                present,
+                acl -> Stream.of(atSource, own, seen, withheld).noneMatch(acls -> acls.contains(acl))
+                        && !isShared(acl)));
+        return Set.copyOf(only(lifted, onlyHere::hasAllowBlockedBy));
+    }
+
+    /**
+     * The literal DENYs that the source has removed, and that stay because they block an ALLOW that only this cluster has. The operator may
+     * rely on them: {@code kafka-acls.sh --add} sends no request for an ACL that is listed.
+     */
+    Set<AclBinding> neededDenials() {
+        return needed;
     }
 
     /** Release 0.5.0 took revocations at the source for fences, and followed nothing after a switch. These differences stay. */
@@ -135,21 +167,23 @@ final class AclPlan {
         if (hasEnded()) {
             return new AclChange(List.of(), List.of());
         }
-        Acls forms = new Acls(wanted);
-        Predicate<AclBinding> isReplaced =
-                acl -> forms.on(acl.pattern()).anyMatch(form -> form.entry().equals(acl.entry()));
         return new AclChange(
                 only(
                         wanted,
                         acl -> !present.contains(acl)
                                 && !seen.contains(acl)
                                 && (!isFinal(acl) || scope.narrow(acl).stream().anyMatch(own::contains))),
-                only(present, acl -> isObsolete(acl) && (!isFinal(acl) || isReplaced.test(acl)) && !isShared(acl)));
+                only(present, acl -> isObsolete(acl) && (!isFinal(acl) || isReplaced(acl)) && !isShared(acl)));
+    }
+
+    private boolean isReplaced(AclBinding acl) {
+        return forms.on(acl.pattern()).anyMatch(form -> form.entry().equals(acl.entry()));
     }
 
     /** An ACL that an operator has created goes only if the source has revoked it, it allows nothing outside the link, and it is not withheld instead. */
     private boolean isObsolete(AclBinding acl) {
         return !wanted.contains(acl)
+                && !needed.contains(acl)
                 && (own.contains(acl)
                         || (isRevokedAtSource(acl)
                                 && scope.narrow(acl).equals(List.of(acl))

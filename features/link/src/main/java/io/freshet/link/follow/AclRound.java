@@ -125,7 +125,12 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
                         }
                     }
                 },
-                acls -> copied.delete(local, acls));
+                acls -> {
+                    copied.delete(local, acls);
+                    AclCommands.of("--add", AclPlan.only(acls, acl -> !Acls.isAllow(acl)))
+                            .forEach(command -> LOG.warn(
+                                    "Link {} removed a copied DENY. To restore it, run: {}", link.name(), command));
+                });
     }
 
     /** At a source that requires authentication, {@code User:*} does not include anonymous clients. Here it may. */
@@ -163,6 +168,10 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
                         : FollowStatus.STILL_GRANTED + " To revoke it here too, for all topics and groups, run: ",
                 "--remove",
                 plan.grantedHere());
+        note(
+                "A DENY that the source has removed stays, because it blocks an ALLOW that only this cluster has. To grant that access, run: ",
+                "--remove",
+                plan.neededDenials());
         noteKept(plan.kept());
         if (!next.scoped().isEmpty()) {
             findings.note(

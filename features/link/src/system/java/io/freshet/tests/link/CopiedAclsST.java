@@ -205,6 +205,42 @@ class CopiedAclsST {
         }
     }
 
+    @Test
+    void finishWithoutAWayBackAppliesTheLatestRevocationsOrWarns() throws Exception {
+        AclBinding allow = read("eve", "lab", PREFIXED);
+        AclBinding kept = read("bob", "lab", PREFIXED);
+        try (LinkedCluster cluster =
+                new LinkedCluster(directory.resolve("freshet"), 1, settings(StandardAuthorizer.class))) {
+            LinkCommandLine link;
+            String second;
+            try (KafkaProcess lost =
+                    KafkaProcess.start(directory.resolve("kafka"), settings(StandardAuthorizer.class))) {
+                String first = lost.createTopic("lab", 1, Map.of());
+                second = lost.createTopic("lab", 1, Map.of());
+                lost.admin().createAcls(List.of(allow, kept)).all().get();
+                link = new LinkCommandLine(cluster.bootstrap());
+                link.succeed("create", "--source", lost.bootstrap());
+                link.succeed("add", "--topics", "lab.*", "--acls");
+                awaitAcls(cluster.admin(), allow, kept);
+                link.succeed("switch", "--quiet-period", "1s", "--accept", "access");
+
+                lost.admin().deleteAcls(List.of(allow.toFilter())).all().get();
+                awaitAcls(lost.admin(), kept);
+
+                assertThat(link.run("finish", "--topics", first, "--accept", "way-back")
+                                .output())
+                        .contains("The topics are finished")
+                        .doesNotContain("may still grant");
+                assertThat(matching(cluster.admin(), first)).containsExactly(kept);
+            }
+
+            assertThat(link.run("finish", "--topics", second, "--accept", "topics,groups,schemas,way-back")
+                            .output())
+                    .contains("The topics are finished", "may still grant what the source has revoked");
+            awaitAcls(cluster.admin(), kept);
+        }
+    }
+
     private static Collection<AclBinding> matching(Admin admin, String topic) throws Exception {
         var pattern = new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.MATCH);
         return admin.describeAcls(new AclBindingFilter(pattern, AccessControlEntryFilter.ANY))

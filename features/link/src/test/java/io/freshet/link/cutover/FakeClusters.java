@@ -191,6 +191,11 @@ final class FakeClusters implements Clusters, Clock {
     }
 
     @Override
+    public CompletableFuture<List<String>> followAcls(Link link) {
+        return done(List.of());
+    }
+
+    @Override
     public CompletableFuture<Boolean> endScopes(Link link, boolean keepsAcls) {
         return done(true);
     }

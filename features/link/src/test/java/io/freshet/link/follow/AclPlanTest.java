@@ -279,6 +279,39 @@ class AclPlanTest {
         assertThat(ledger.withheld()).isEqualTo(AclLedger.fingerprints(here)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDenyStaysWhileItBlocksAnAllowThatOnlyThisClusterHas(boolean isScoped) {
+        scopes = isScoped;
+        here.addAll(acls("ALLOW eve READ TOPIC orders+"));
+        source.addAll(acls(
+                "DENY eve ALL TOPIC orders-a",
+                "DENY eve WRITE TOPIC orders-b",
+                "DENY eve READ TOPIC orders-own",
+                "DENY bob READ TOPIC orders-a"));
+        settle();
+
+        source.clear();
+
+        assertThat(settle().neededDenials()).containsExactlyElementsOf(acls("DENY eve ALL TOPIC orders-a"));
+        assertHere("ALLOW eve READ TOPIC orders+", "DENY eve ALL TOPIC orders-a");
+
+        remove(here, "ALLOW eve READ TOPIC orders+");
+        settle();
+        assertHere();
+    }
+
+    @Test
+    void aDenyGoesIfOnlyTheSourceGrantsWhatItBlocks() {
+        source.addAll(acls("ALLOW eve READ TOPIC orders+", "DENY eve READ TOPIC orders-a"));
+        settle();
+
+        remove(source, "DENY eve READ TOPIC orders-a");
+        settle();
+
+        assertHere("ALLOW eve READ TOPIC orders+");
+    }
+
     /** It has kept the fenced ACL of shop. Eve's copy for the switched topic was revoked here. */
     private void copyAsEarlierRelease() {
         source.addAll(acls("ALLOW bob READ TOPIC orders+", "ALLOW eve READ TOPIC *"));

@@ -116,7 +116,32 @@ final class AclModel {
 
     private boolean isRevokedAtSource(AclBinding acl) {
         boolean isShared = seen.contains(acl) && isAllow(acl) && isLiteral(acl) && isSelected(acl);
-        return !atSource.contains(acl) && !isFinal(acl) && (copies.contains(acl) || isShared);
+        return !atSource.contains(acl) && !isFinal(acl) && (copies.contains(acl) || isShared) && !isNeeded(acl);
+    }
+
+    /** A literal DENY stays while it blocks an ALLOW that only Freshet has, unless the source has the same entry in a wider form. */
+    private boolean isNeeded(AclBinding deny) {
+        ResourceType type = deny.pattern().resourceType();
+        String name = deny.pattern().name();
+        return !isAllow(deny)
+                && isLiteral(deny)
+                && link.has(type, name)
+                && atSource.stream().noneMatch(acl -> acl.entry().equals(deny.entry()) && applies(acl, type, name))
+                && here.stream()
+                        .filter(acl ->
+                                Stream.of(atSource, copies, seen, withheld).noneMatch(acls -> acls.contains(acl)))
+                        .anyMatch(acl -> isAllow(acl) && applies(acl, type, name) && blocks(deny, acl));
+    }
+
+    private static boolean blocks(AclBinding deny, AclBinding allow) {
+        return overlap(deny.entry().principal(), allow.entry().principal(), EVERYONE)
+                && overlap(deny.entry().host(), allow.entry().host(), "*")
+                && (deny.entry().operation() == AclOperation.ALL
+                        || includes(allow, deny.entry().operation()));
+    }
+
+    private static boolean overlap(String one, String other, String wildcard) {
+        return one.equals(other) || one.equals(wildcard) || other.equals(wildcard);
     }
 
     private boolean isSelected(AclBinding acl) {
