@@ -32,7 +32,8 @@ final class Commands {
                     + " if it is for groups, or also covers an unfinished topic. Keep those of the applications that have moved.";
 
     static final String COMPARE_ACLS =
-            " This cluster may still grant what the source has revoked; review the ACLs with kafka-acls.sh --list.";
+            " The source's ACLs could not be copied, so this cluster may still grant what the source has revoked."
+                    + " Review the ACLs with kafka-acls.sh --list.";
 
     private final PhaseChanges changes;
     private final Clusters clusters;

@@ -2,6 +2,8 @@
 package io.freshet.link.follow;
 
 import io.freshet.broker.authorization.AclScopes;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.link.access.AclCommands;
 import io.freshet.link.access.Acls;
 import io.freshet.link.access.Fence;
@@ -21,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeAclsOptions;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,9 +63,19 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
     }
 
     private static Collection<AclBinding> describe(Admin source) {
-        return Calls.await(
-                source.describeAcls(AclBindingFilter.ANY, new DescribeAclsOptions().timeoutMs(Calls.TIMEOUT_MS))
-                        .values());
+        try {
+            return Calls.await(
+                    source.describeAcls(AclBindingFilter.ANY, new DescribeAclsOptions().timeoutMs(Calls.TIMEOUT_MS))
+                            .values());
+        } catch (FreshetException e) {
+            if (e.getCause() instanceof ClusterAuthorizationException) {
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        "the link's user needs Describe on the source cluster; grant it there",
+                        e);
+            }
+            throw e;
+        }
     }
 
     private AclPlan plan(Collection<AclBinding> atSource, Links seen, List<LinkedTopic> topics, boolean keepsForms) {

@@ -12,6 +12,7 @@ import io.freshet.link.state.Links;
 import io.freshet.metadata.FreshetVersion;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -153,7 +154,7 @@ public record CopiedAcls(LinkContext context, Link link) {
             Set<String> covering = scopes.linksOf(resource.resourceType(), resource.name());
             Map<AclBinding, Boolean> known = applies.computeIfAbsent(covering, _ -> new HashMap<>());
             acls.on(resource)
-                    .filter(acl -> !known.computeIfAbsent(acl, _ -> scopes.applies(acl, covering)))
+                    .filter(acl -> !known.computeIfAbsent(acl, _ -> isUnaffected(scopes, acl, covering)))
                     .forEach(acl ->
                             reach.computeIfAbsent(acl, _ -> new ArrayList<>()).add(resource.name()));
         });
@@ -163,6 +164,15 @@ public record CopiedAcls(LinkContext context, Link link) {
                 .filter(withheld())
                 .forEach(acl -> reach.putIfAbsent(acl, List.of("the selected groups that it matches")));
         return reach;
+    }
+
+    /** Whether {@link #release} leaves the ACL's effect on a resource of these links as it is. */
+    private boolean isUnaffected(AclScopes scopes, AclBinding acl, Set<String> covering) {
+        Set<String> withholding = scopes.linksWithholding(acl);
+        return scopes.applies(acl, covering)
+                || (withholding.contains(link.name())
+                        && covering.stream()
+                                .anyMatch(other -> !other.equals(link.name()) && withholding.contains(other)));
     }
 
     /** This cluster's topics, and the groups. */
@@ -178,9 +188,22 @@ public record CopiedAcls(LinkContext context, Link link) {
     public void release() {
         update(seen -> {
             AclLedger now = AclLedger.of(seen, link.name());
-            AclLedger next = now.ended(present());
-            return next.equals(now) || store(seen, next, now.scoped());
+            Set<AclBinding> present = present();
+            AclLedger next = now.ended(present);
+            AclScopes scopes = new AclScopes(context.broker().metadata().links());
+            List<AclBinding> released =
+                    AclPlan.only(AclLedger.among(present, now.scoped()), acl -> !isOnlyForOthers(scopes, acl));
+            return next.equals(now) || store(seen, next, AclLedger.fingerprints(released));
         });
+    }
+
+    /** A link also copies the DENYs of other links' resources. Those links go on following them. */
+    private boolean isOnlyForOthers(AclScopes scopes, AclBinding acl) {
+        ResourcePattern pattern = acl.pattern();
+        Set<String> covering = scopes.linksOf(pattern.resourceType(), pattern.name());
+        return Acls.prefixOf(pattern) == null
+                && !covering.contains(link.name())
+                && !Collections.disjoint(covering, scopes.linksOf(acl));
     }
 
     /** Deletes the scoped or narrowed copies that no other link needs. */

@@ -183,6 +183,41 @@ class CopiedAclsST {
     }
 
     @Test
+    void aFinishedLinkLeavesTheAclsOfAnotherLinksTopicToThatLink() throws Exception {
+        try (LinkedCluster cluster = new LinkedCluster(directory, 1, settings(StandardAuthorizer.class))) {
+            OwnLink first = OwnLink.create("ops-first", source, cluster);
+            OwnLink second = OwnLink.create("ops-second", source, cluster);
+            var partition = second.topicWith(1);
+            first.add(first.topicWith(1));
+            second.add(partition);
+            AclBinding inBoth = read("bob", "ops-second", PREFIXED);
+            AclBinding deny = new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, partition.topic(), LITERAL),
+                    new AccessControlEntry("User:eve", "*", AclOperation.READ, AclPermissionType.DENY));
+            cluster.admin().createAcls(List.of(inBoth)).all().get();
+            source.admin().createAcls(List.of(inBoth, deny)).all().get();
+            awaitAcls(source.admin(), inBoth, deny);
+            for (OwnLink link : List.of(second, first)) {
+                link.change(
+                        "add",
+                        new LinkRequests.Add(link.name(), new Link.Selection(List.of(), List.of(), true, false)));
+                eventually(() -> assertThat(link.status().notes().toString()).contains("1 copied ACLs"));
+            }
+            source.admin().deleteAcls(List.of(inBoth.toFilter())).all().get();
+            for (OwnLink link : List.of(second, first)) {
+                eventually(
+                        () -> assertThat(link.status().notes().toString()).contains("applies only outside the link"));
+            }
+            first.succeed("switch", Gate.ACCESS);
+            first.succeed("finish");
+
+            source.admin().deleteAcls(List.of(deny.toFilter())).all().get();
+
+            awaitAcls(cluster.admin(), inBoth);
+        }
+    }
+
+    @Test
     void kafkasToolTakesOverACopiedDeny() throws Exception {
         String topic = source.createTopic("tax", 1, Map.of());
         AclBinding allow = read("eve", "tax", PREFIXED);
