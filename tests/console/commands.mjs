@@ -26,8 +26,9 @@ async function go(route) {
 }
 
 /** A consumer runs until it has printed `until`. A command with `rejection` must reach the cluster and fail with that message. */
-async function run(text, { input = "", until, rejection, edit = (same) => same } = {}) {
-  const shell = spawn("bash", ["-c", edit(text)], { cwd, detached: true, env: { ...process.env, PASSWORD: NEW_PASSWORD } });
+async function run(text, { input, until, rejection, edit = (same) => same } = {}) {
+  const stdio = [input ? "pipe" : "ignore", "pipe", "pipe"]; // a write fails if the shell has already exited
+  const shell = spawn("bash", ["-c", edit(text)], { cwd, stdio, detached: true, env: { ...process.env, PASSWORD: NEW_PASSWORD } });
   const stop = () => process.kill(-shell.pid);
   const timer = setTimeout(stop, 90_000);
   let output = "";
@@ -38,7 +39,7 @@ async function run(text, { input = "", until, rejection, edit = (same) => same }
   };
   shell.stdout.on("data", collect);
   shell.stderr.on("data", collect);
-  shell.stdin.end(input);
+  shell.stdin?.end(input);
   const [code] = await once(shell, "close");
   clearTimeout(timer);
   console.log(`$ ${text}\n${output.slice(0, 400)}`);
