@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.ReadingGroup.Library;
 import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
@@ -160,6 +161,7 @@ class UndeleteST {
 
     @Test
     @LongRun
+    @Expects("deleted topics .*CoordinatorLoadInProgressException") // DeletedTopicOffsets moves them after the load
     void aDeletionAfterALeaderIsKilledSurvivesARestartOfTheCluster() throws Exception {
         int leader = admin.describeTopics(List.of(TOPIC))
                 .allTopicNames()
