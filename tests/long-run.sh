@@ -39,7 +39,8 @@ system_tests() {
 run_system() {
   local classes
   classes=$(grep -rlx --include='*.java' ' *@LongRun' tests/src features | sed 's|.*/||; s|\.java$||' | grep -vx SoakST | paste -sd,)
-  system_tests "$classes" -Dtest.tags=long
+  # ClientMatrixST takes half an hour, and must not be the last class to start.
+  system_tests "$classes" -Dtest.tags=long -Dtest.order=reversealphabetical
 }
 run_soak() {
   # Tracking every buffer takes a stack trace each. The history checker keeps the records of a round in memory.

@@ -14,6 +14,7 @@
   <properties>
     <!-- -Dtest.forks=1 runs one test class at a time. -->
     <test.forks>2</test.forks>
+    <test.order>alphabetical</test.order>
     <!-- The shards of .ci/run select executions with these properties. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -132,7 +133,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <runOrder>alphabetical</runOrder>
+          <runOrder>${test.order}</runOrder>
           <systemPropertyVariables>
             <freshet.dist>${project.basedir}/../bin/target/freshet-${project.version}/freshet-${project.version}</freshet.dist>
           </systemPropertyVariables>
