@@ -3,11 +3,18 @@
 
 Usage: group_reader.py BOOTSTRAP TOPIC GROUP PROTOCOL
 """
+import os
 import select
 import signal
 import sys
 
 from confluent_kafka import Consumer
+
+
+def write_line(text):
+    """librdkafka's threads log to the same pipe. With PYTHONUNBUFFERED, print() writes a line in parts, and they could split it."""
+    os.write(sys.stdout.fileno(), f"{text}\n".encode())
+
 
 bootstrap, topic, group, protocol = sys.argv[1:]
 consumer = Consumer({
@@ -28,7 +35,7 @@ while not signals and not select.select([sys.stdin], [], [], 0)[0]:
     if record is None:
         continue
     if record.error():
-        print(record.error(), file=sys.stderr, flush=True)
+        write_line(record.error())
     elif record.key() is None:
-        print(record.partition(), record.offset(), flush=True)
+        write_line(f"{record.partition()} {record.offset()}")
 consumer.close()

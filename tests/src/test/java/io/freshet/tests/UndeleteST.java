@@ -257,7 +257,9 @@ class UndeleteST {
                     await().atMost(TIMEOUT)
                             .pollDelay(Duration.ZERO)
                             .untilAsserted(() -> assertThat(group.firstUnreadOffset(partition.partition()))
-                                    .as("first unread offset of %s in %s", group.id(), partition)
+                                    .as(
+                                            "first unread offset of %s in %s, which it has read up to %d",
+                                            group.id(), partition, group.endOffset(partition.partition()))
                                     .isEqualTo(endOffset));
                 }
             });
