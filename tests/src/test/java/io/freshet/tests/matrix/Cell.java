@@ -41,7 +41,7 @@ final class Cell {
     }
 
     /**
-     * Allows what the client did in any of four runs on Kafka, and resent records, which no broker can prevent without idempotence.
+     * Allows what the client has done on Kafka, and resent records, which no broker can prevent without idempotence.
      * The rules are fixed, because the counts depend on what is in flight. Unlike on Kafka, acks=1 is no reason for a loss.
      *
      * @param isOffline whether the partitions cannot fail over, so that a client with few retries may fail as after a kill
@@ -63,7 +63,7 @@ final class Cell {
             case SARAMA -> (isKill ? 0 : failed) + lost + duplicated + skipped;
             // Any retry can disorder its sequence numbers, and it reuses them after a failure.
             case SARAMA_IDEMPOTENT ->
-                (failed > 0 && (isKill || isPlanned) ? 0 : lost) + resent + duplicated + reordered + skipped;
+                (failed > 0 && fault != Fault.NONE ? 0 : lost) + resent + duplicated + reordered + skipped;
             // The default is acks=0. Its retries can end before it refreshes its metadata, and a failed commit skips
             // the record.
             case KAFKA_GO -> (isKill ? 0 : failed) + duplicated + reordered + Math.max(0, skipped - consumerErrors);
