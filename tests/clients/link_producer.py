@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """An idempotent librdkafka producer that a test drives. Usage: link_producer.py BOOTSTRAP TOPIC
 
-Each input line has PARTITION:VALUE pairs. The output line has their offsets, or -1 for a record that failed.
+Each input line has PARTITION:VALUE pairs. The output line has their offsets. A record has -1 if its request timed out, and the
+response to a later batch confirmed it. The program exits if a record fails.
 """
 import sys
 
@@ -15,8 +16,8 @@ for line in sys.stdin:
     for index, (partition, value) in enumerate(pairs):
         def report(error, message, index=index):
             if error is not None:
-                print(error, file=sys.stderr)
-            elif message.offset() is not None:
+                sys.exit(f"A record has failed: {error}")
+            if message.offset() is not None:
                 offsets[index] = message.offset()
 
         producer.produce(sys.argv[2], value.encode(), partition=int(partition), on_delivery=report)

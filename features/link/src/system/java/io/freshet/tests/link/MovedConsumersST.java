@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.command.local.LocalZones;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,6 +249,7 @@ class MovedConsumersST {
 
     @Test
     @LongRun
+    @Expects("Partition end offset fetch failed") // for the lag of the other tests' share groups
     void aConsumerWaitsForALostSourceAndThenContinuesAtTheEndOfTheCopy() throws Exception {
         OwnLink link = OwnLink.create("lost", source, cluster);
         link.limit(1);

@@ -69,9 +69,6 @@ final class MovedProducer extends MovedClient {
         }
         history.add(process, Type.INVOKE, Function.SEND, steps);
         List<Long> offsets = sender.send(values);
-        if (offsets.contains(Step.UNKNOWN)) {
-            throw new IllegalStateException(name + " got no offset for some records: " + offsets);
-        }
         for (int i = 0; i < RECORDS_PER_ROUND; i++) {
             steps.set(
                     i,

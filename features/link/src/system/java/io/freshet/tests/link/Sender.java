@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.freshet.tests.checker.Step;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 interface Sender extends AutoCloseable {
     record Value(int partition, long value) {}
 
-    /** Waits for all responses, and returns the offsets; {@link Step#UNKNOWN} if a record has none. */
+    /** Waits until all records are acknowledged, and returns the offsets; {@link Step#UNKNOWN} if the client reports none. */
     List<Long> send(List<Value> values) throws IOException, InterruptedException, ExecutionException;
 
     @Override
@@ -59,6 +61,7 @@ interface Sender extends AutoCloseable {
                     .toList();
             List<Long> offsets = new ArrayList<>();
             for (Future<RecordMetadata> response : responses) {
+                assertThat(response.get().hasOffset()).as("has an offset").isTrue();
                 offsets.add(response.get().offset());
             }
             return offsets;
