@@ -178,6 +178,7 @@ class FollowingST {
         awaitRound();
 
         assertThat(committed(group, partition).offset()).isEqualTo(5);
+        cluster.setPhase(partition.topic(), Phase.FINISHED); // or the next leader reports it during another test
     }
 
     @Test

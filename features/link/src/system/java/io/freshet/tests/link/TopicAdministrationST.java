@@ -197,6 +197,7 @@ class TopicAdministrationST {
         writeTen(cluster.bootstrap(), topic);
         assertThat(purge(topic, 30)).isEqualTo(30);
         assertThat(startOffset(source.admin(), topic)).isZero();
+        cluster.setPhase(topic, Phase.FINISHED); // or the next leader reports it during another test
     }
 
     @Test
