@@ -123,7 +123,9 @@ class WalStoreProcessST {
                 .credentialsProvider(
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("access", "secretsecret")))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                // Without retries, a request would fail on a pooled connection that the server has just closed.
+                .overrideConfiguration(
+                        c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()).putHeader("Connection", "close"))
                 .build();
     }
 }
