@@ -66,7 +66,11 @@ final class Cell {
                 (failed > 0 && fault != Fault.NONE ? 0 : lost) + resent + duplicated + reordered + skipped;
             // The default is acks=0. Its retries can end before it refreshes its metadata, and a failed commit skips
             // the record.
-            case KAFKA_GO -> (isKill ? 0 : failed) + duplicated + reordered + Math.max(0, skipped - consumerErrors);
+            case KAFKA_GO ->
+                (isKill || fault == Fault.ROLLING_RESTART ? 0 : failed)
+                        + duplicated
+                        + reordered
+                        + Math.max(0, skipped - consumerErrors);
             case KAFKA_GO_ACKS_ALL ->
                 (isKill || isPlanned ? 0 : failed)
                         + lost
