@@ -67,7 +67,7 @@ final class Cell {
             // The default is acks=0. Its retries can end before it refreshes its metadata, and a failed commit skips
             // the record.
             case KAFKA_GO ->
-                (isKill || fault == Fault.ROLLING_RESTART ? 0 : failed)
+                (isKill || failedOnlyAtStoppedBrokers() ? 0 : failed)
                         + duplicated
                         + reordered
                         + Math.max(0, skipped - consumerErrors);
@@ -83,6 +83,12 @@ final class Cell {
                 (isOffline ? 0 : failed) + (fault == Fault.NONE ? duplicated : 0) + reordered + skipped;
         };
         return unexpected == 0;
+    }
+
+    private boolean failedOnlyAtStoppedBrokers() {
+        return fault == Fault.ROLLING_RESTART
+                && reasons.stream()
+                        .allMatch(reason -> reason.startsWith("consumer ") || reason.endsWith("connection refused"));
     }
 
     @Override
