@@ -156,6 +156,9 @@ final class ClientProcess implements AutoCloseable {
         for (Sent record : records.subList(0, mark)) {
             record.cell.sent++;
             record.cell.failed += record.isAcked ? 0 : 1;
+            if (!record.isAcked && !record.isFailed) {
+                record.cell.reasons.add("no response");
+            }
             record.cell.lost += (record.isAcked || record.reads > 0) && record.copies == 0 ? 1 : 0;
             record.cell.resent += record.copies > 1 && record.wasInFlight ? 1 : 0;
             record.cell.duplicated += record.copies > 1 && !record.wasInFlight ? 1 : 0;
